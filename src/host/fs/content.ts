@@ -10,7 +10,7 @@ import { readSync, type BigIntStats } from 'node:fs';
 import { createHash } from 'node:crypto';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errnoOf, outageOf, storeError } from '../../base/errors/errors.ts';
+import { errnoOf, outageOf, storeError, type FlockstepError } from '../../base/errors/errors.ts';
 import type { ContentFacts, ContentRefusal } from '../../base/ports/output-files.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { OWN_NAME_TIMEOUT_MS } from '../../base/records/limits.ts';
@@ -146,15 +146,18 @@ export const hashFile = (
 export const isUnknown = (found: ContentFacts | ContentRefusal): found is ContentRefusal =>
   found.kind === 'unreadable' && isFileSystemFault(found.errno ?? '');
 
+/** The error for a refusal that `isUnknown` accepts. */
+export const readErrorOf = (
+  path: string | Buffer,
+  { text, errno }: ContentRefusal,
+): FlockstepError =>
+  storeError('read', String(path), Object.assign(new Error(text), { code: errno }));
+
 /** Like `hashFile`, but throws E_STORE if the file system fails. */
 export const hashFileOrThrow: typeof hashFile = async (path, options) => {
   const found = await hashFile(path, options);
-  if (!isUnknown(found)) return found;
-  throw storeError(
-    'read',
-    String(path),
-    Object.assign(new Error(found.text), { code: found.errno }),
-  );
+  if (isUnknown(found)) throw readErrorOf(path, found);
+  return found;
 };
 
 /** The content digest of the file at `path`; null if it is not a readable file. Throws E_STORE. */

@@ -11,14 +11,15 @@
  * result.
  */
 import type { BigIntStats } from 'node:fs';
-import { hashFile, isUnknown } from '../../fs/content.ts';
+import { hashFile, isUnknown, readErrorOf } from '../../fs/content.ts';
 import { isUnchanged } from '../../fs/file-stamp.ts';
 import { statAsync } from '../../fs/input-calls.ts';
-import { isAbsent } from '../../fs/presence.ts';
+import { isAbsent, isServerError, retryInputRead } from '../../fs/presence.ts';
 import { Batcher } from '../../../base/async/queues.ts';
 import { ABSENT_PROGRAM, CHANGED_PROGRAM_DIGEST } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
-import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { bytesOfText, escapeRawBytes, textOfBytes } from '../../../base/strings/bytes.ts';
+import { storeError, type FlockstepError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** A version of a program: its state during a period in which its file did not change. */
@@ -30,15 +31,22 @@ export interface ProgramVersion {
   /** The file's digest, or null if this host cannot read it. */
   readonly sha256: Promise<string | null>;
   hasFailed?: boolean;
+  /** The file error that has prevented the read, if any. */
+  readError?: FlockstepError;
 }
 
 /**
  * Stats a program. During a file system outage it returns `last`, and a later poll detects any
  * change.
  */
-const statusAt = (path: Buffer, last: BigIntStats | null): Promise<BigIntStats | null> =>
-  statAsync(path).catch((error: unknown) => {
+const statusAt = (
+  path: Buffer,
+  last: BigIntStats | null,
+  onError?: (error: FlockstepError) => void,
+): Promise<BigIntStats | null> =>
+  retryInputRead(() => statAsync(path)).catch((error: unknown) => {
     ignoreFailure(error);
+    if (isServerError(error)) onError?.(storeError('cannot examine', textOfBytes(path), error));
     return isAbsent(error) ? null : last;
   });
 
@@ -47,16 +55,26 @@ const statusAt = (path: Buffer, last: BigIntStats | null): Promise<BigIntStats |
  * found in PATH), null if the file is forbidden, and CHANGED_PROGRAM_DIGEST if it vanished,
  * changed or failed during the read.
  */
-const digestOf = async (path: Buffer, status: BigIntStats | null): Promise<string | null> => {
+const digestOf = async (
+  path: Buffer,
+  status: BigIntStats | null,
+  onError: (error: FlockstepError) => void,
+): Promise<string | null> => {
   if (path.length === 0) return ABSENT_PROGRAM;
   const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
-  if (found.kind === 'unreadable' && !isUnknown(found)) return null;
-  const isStable = found.kind === 'content' && isUnchanged(status, await statusAt(path, status));
-  return isStable ? found.sha256 : CHANGED_PROGRAM_DIGEST;
+  if (found.kind === 'content') {
+    const isStable = isUnchanged(status, await statusAt(path, status));
+    return isStable ? found.sha256 : CHANGED_PROGRAM_DIGEST;
+  }
+  if (found.kind !== 'unreadable') return CHANGED_PROGRAM_DIGEST;
+  if (!isUnknown(found)) return null;
+  onError(readErrorOf(path, found));
+  return CHANGED_PROGRAM_DIGEST;
 };
 
 const versionAt = (name: string, path: Buffer, status: BigIntStats | null): ProgramVersion => {
-  const sha256 = digestOf(path, status).then((digest) => {
+  const noteError = (error: FlockstepError): void => void (version.readError = error);
+  const sha256 = digestOf(path, status, noteError).then((digest) => {
     version.hasFailed = digest === CHANGED_PROGRAM_DIGEST && status?.isFile() === true;
     return digest;
   });
@@ -70,6 +88,8 @@ export class ProgramFileWatch {
   /** Resolves when the most recently requested poll has finished. */
   lastPoll: Promise<void>;
   private readonly files: Promise<ReadonlyMap<string, string>>;
+  /** A file error that has kept the last poll from examining a program. */
+  private pollError: FlockstepError | undefined;
   private readonly polls = new Batcher(() => this.update());
 
   /**
@@ -89,11 +109,20 @@ export class ProgramFileWatch {
     return (this.lastPoll = this.polls.add(''));
   }
 
+  /** Throws if a file error has hidden the current version of a program from the last poll. */
+  async throwIfUnknown(): Promise<void> {
+    const { versions, pollError } = this;
+    await Promise.all(versions.map(({ sha256 }) => sha256));
+    const error = pollError ?? versions.find(({ readError }) => readError)?.readError;
+    if (error !== undefined) throw error;
+  }
+
   private async update(): Promise<void> {
+    const errors: FlockstepError[] = [];
     const now = [...(await this.files)].map(async ([name, file], at) => {
       const version = this.versions[at];
       const path = version?.path ?? bytesOfText(file);
-      const status = await statusAt(path, version?.status ?? null);
+      const status = await statusAt(path, version?.status ?? null, (error) => errors.push(error));
       // A file whose read has failed is read again, although its status is the same.
       const isUnread = version?.hasFailed === true;
       if (version === undefined || isUnread || !isUnchanged(version.status, status))
@@ -102,6 +131,7 @@ export class ProgramFileWatch {
       return version;
     });
     this.versions = await Promise.all(now);
+    [this.pollError] = errors;
   }
 
   /**
