@@ -4,7 +4,7 @@
  * directory. Afterwards it is in `files/` or, if the attempt has no result record, next to the log.
  */
 import { join } from 'node:path';
-import { hashFile } from '../../../host/fs/content.ts';
+import { hashFileOrThrow } from '../../../host/fs/content.ts';
 import { existsNow } from '../../../host/fs/file-stamp.ts';
 import { readFilePart } from '../../../host/fs/read.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -97,7 +97,7 @@ class LongStream {
     const file = record?.[stream].file;
     if (file === undefined) return null;
     const path = join(output, outputLayout.file(file.sha256));
-    const found = await hashFile(path, { maxBytes: file.bytes });
+    const found = await hashFileOrThrow(path, { maxBytes: file.bytes });
     this.stored = found.kind === 'content' && found.sha256 === file.sha256 ? path : null;
     return this.stored;
   }

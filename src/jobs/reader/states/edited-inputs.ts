@@ -13,7 +13,7 @@ import { inputFileOf, valuesOf } from '../../../base/records/items/values.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { identityRuleOf } from '../../../base/records/legacy/identity-rule.ts';
 import { JOB } from '../../../base/records/record-kinds.ts';
-import { hashFile, sha256OfFile } from '../../../host/fs/content.ts';
+import { hashFileOrThrow, sha256OfFile } from '../../../host/fs/content.ts';
 import { unescapeName } from '../../../host/fs/file-names.ts';
 import { fileStatusOf, freshStatusAsync, type FileStatus } from '../../../host/fs/file-stamp.ts';
 import { isOncePerContent } from '../../../host/inputs/files/entry.ts';
@@ -157,7 +157,7 @@ export class EditedInputs {
   ): Promise<string | null> {
     const [path, recorded] = [unescapeName(name), contentOf(current)];
     let status: FileStatus | undefined;
-    const small = await hashFile(path, {
+    const small = await hashFileOrThrow(path, {
       maxBytes: BLOCK_BYTES,
       follow: true,
       onStatus: (opened) => (status = fileStatusOf(opened)),
