@@ -17,6 +17,7 @@ const ALWAYS_TRIED: Readonly<Record<string, readonly string[]>> = {
   'first-makes': ['single drop EDQUOT write ./res/p 1'],
   'edited-script': [
     'lasting fail EIO read ./tool.sh 1',
+    'lasting fail ESTALE read ./tool.sh 2',
     'lasting fail ESTALE link ./job/.flockstep/epochs/#/evidence/#.#.json 1',
   ],
   executor: [
@@ -24,6 +25,7 @@ const ALWAYS_TRIED: Readonly<Record<string, readonly string[]>> = {
     'lasting fail ESTALE close ./factor 2',
     'lasting fail EIO open ./job/python/environment.json 1',
   ],
+  'edited-input': ['lasting fail EIO read ./in/p 1'],
   report: ['single fail EIO stat ./report.html 2', 'lasting fail EIO open ./job 1'],
   gc: ['lasting fail ESTALE read ./job/results/#/#.json 1'],
   lock: ['lasting fail ESTALE list ./shelf 1'],

@@ -61,6 +61,15 @@ except (flockstep.FlockstepError, EOFError) as error:
     sys.exit(69)
 END`;
 
+/** A table of results must fail after this edit, even if a fault hides the edited file. */
+const outdatedAfter = (runAndEdit: string): Scenario => ({
+  setup: `${INPUTS}; ${runAndEdit}`,
+  command: 'flockstep results job --columns input,status --csv',
+  status: 1,
+  shows: ['p,done', 'q,done'],
+  skipsCoordination: true,
+});
+
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'first-run': {
     setup: 'mkdir -p in/sub; echo alpha >in/sub/p',
@@ -139,6 +148,14 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     status: 1,
     shows: ['p,done', 'q,done'],
   },
+  'edited-input': outdatedAfter(`${RUN} -- cat {}; echo omega >in/p`),
+  'edited-data': outdatedAfter(
+    `mkdir ref; echo 1 >ref/v; ${RUN} -- grep -r . {} ref; echo 2 >ref/v`,
+  ),
+  'edited-helper': outdatedAfter(
+    `echo '. ./lib.sh' >tool.sh; echo : >lib.sh; ${RUN} -- sh tool.sh {}; echo true >lib.sh`,
+  ),
+  'lost-makes': { ...outdatedAfter(`${COPY}; rm res/p; : >res/q`), shows: ['input,status'] },
   'edited-list': {
     setup: 'echo p >list; flockstep run --output job -- echo {} :::: list; echo q >>list',
     command: 'flockstep results job --print',

@@ -228,9 +228,12 @@ export class Trials {
     const [, seconds] = /try again in (\d+) s/.exec(again.stderr) ?? [];
     if (seconds !== undefined)
       again = await this.#workshop.shell(`sleep ${seconds}; sleep 1; ${advised}`, project);
-    // A failed item may have left its output, which this command then skips.
-    if (advised !== script && again.stderr.includes('pass --clean'))
-      again = await this.#workshop.shell(advised.replace('flockstep run', '$& --clean'), project);
+    // An attempt without a stored result may have left its output, which this command then skips.
+    if (again.stderr.includes('pass --clean'))
+      again = await this.#workshop.shell(
+        script.replace('flockstep run', '$& --retry-failed --clean'),
+        project,
+      );
     if (again.status !== status)
       return [{ kind: 'stuck', detail: `exit status ${again.status}: ${again.stderr}` }];
     const seen = await this.#outcome(project, again);
