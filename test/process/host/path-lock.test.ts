@@ -236,9 +236,11 @@ for (const [language, program] of Object.entries(MANY_LOCKS))
     const threads = (): number => fs.readdirSync(`/proc/${pid}/task`).length;
     await waitUntil(() => threads() < 20, 'the threads of the waits to end');
     process.kill(pid, 'SIGKILL');
+    // The locks come first, because `survivors` misses the shell while it turns into the keeper.
+    const isFree = (lock: string): boolean => fs.readdirSync(lock).join().startsWith('v1,free,');
+    const locks = Array.from({ length: 100 }, (_, number) => join(cwd, `${number}.lock`));
+    await waitUntil(() => locks.every(isFree), 'the release of all locks');
     await waitUntil(() => survivors().length === 0, 'the keeper to exit');
-    for (let number = 0; number < 100; number += 1)
-      assert.match(fs.readdirSync(join(cwd, `${number}.lock`)).join(), /^v1,free,/);
   });
 
 test("Python's FileLock has filelock's interface, and excludes its users @gate", async (context) => {
