@@ -67,7 +67,6 @@ const outdatedAfter = (runAndEdit: string): Scenario => ({
   command: 'flockstep results job --columns input,status --csv',
   status: 1,
   shows: ['p,done', 'q,done'],
-  skipsCoordination: true,
 });
 
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
@@ -142,20 +141,28 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     command: 'flockstep results job --columns input,status,exit --csv >table.csv',
     shows: ['p,done,0', 'q,done,0'],
   },
-  'outdated-table': {
-    setup: `${INPUTS}; echo 'cat $1' >tool.sh; ${RUN} -- sh tool.sh {}; echo 'tac $1' >tool.sh`,
-    command: 'flockstep results job --columns input,status --csv',
-    status: 1,
-    shows: ['p,done', 'q,done'],
+  'outdated-table': outdatedAfter(
+    `echo 'cat $1' >tool.sh; ${RUN} -- sh tool.sh {}; echo 'tac $1' >tool.sh`,
+  ),
+  'edited-input': {
+    ...outdatedAfter(`${RUN} -- cat {}; echo omega >in/p`),
+    skipsCoordination: true,
   },
-  'edited-input': outdatedAfter(`${RUN} -- cat {}; echo omega >in/p`),
-  'edited-data': outdatedAfter(
-    `mkdir ref; echo 1 >ref/v; ${RUN} -- grep -r . {} ref; echo 2 >ref/v`,
-  ),
-  'edited-helper': outdatedAfter(
-    `echo '. ./lib.sh' >tool.sh; echo : >lib.sh; ${RUN} -- sh tool.sh {}; echo true >lib.sh`,
-  ),
-  'lost-makes': { ...outdatedAfter(`${COPY}; rm res/p; : >res/q`), shows: ['input,status'] },
+  'edited-data': {
+    ...outdatedAfter(`mkdir ref; echo 1 >ref/v; ${RUN} -- grep -r . {} ref; echo 2 >ref/v`),
+    skipsCoordination: true,
+  },
+  'edited-helper': {
+    ...outdatedAfter(
+      `echo '. ./lib.sh' >tool.sh; echo : >lib.sh; ${RUN} -- sh tool.sh {}; echo true >lib.sh`,
+    ),
+    skipsCoordination: true,
+  },
+  'lost-makes': {
+    ...outdatedAfter(`${COPY}; rm res/p; : >res/q`),
+    shows: ['input,status'],
+    skipsCoordination: true,
+  },
   'edited-list': {
     setup: 'echo p >list; flockstep run --output job -- echo {} :::: list; echo q >>list',
     command: 'flockstep results job --print',
