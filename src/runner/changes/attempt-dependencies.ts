@@ -198,14 +198,3 @@ export class DependencyRecorder {
     );
   }
 }
-
-/**
- * The programs as they are now, without those that are absent or forbidden. A file error is thrown,
- * because a program that is left out counts as unchanged.
- */
-export const readCurrentPrograms = async (port: DependenciesPort): Promise<Program[]> => {
-  await port.look();
-  await port.throwIfProgramUnknown?.();
-  const programsRun = await port.beginCommand();
-  return (await programsRun()).filter(({ sha256 }) => sha256 !== CHANGED_PROGRAM_DIGEST);
-};

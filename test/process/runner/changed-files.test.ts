@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openHost, readResults, runMaster } from 'flockstep';
-import { readCurrentPrograms } from '../../../src/runner/changes/attempt-dependencies.ts';
 import { command as inProcess } from '../../support/command.ts';
 import { askUntil, flockstep, makeFixture } from '../cli-helpers.ts';
 import { Shell } from '../pipeline-helpers.ts';
@@ -304,7 +303,7 @@ for (const [first, second] of [
       const programs = async () =>
         moment === 'before'
           ? beforeSetup
-          : ports.versions!.setUp!.then(() => readCurrentPrograms(ports.versions!));
+          : ports.versions!.setUp!.then(() => ports.versions!.currentPrograms());
       assert.equal((await runMaster(options, { ...ports, programs })).error, null);
       assert.doesNotMatch(JSON.stringify(await ports.programs!()), /from --setup/);
     }

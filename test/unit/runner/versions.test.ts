@@ -3,9 +3,10 @@
  * the files that an item's values refer to.
  */
 import assert from 'node:assert/strict';
+import { Hash } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
 import { Rechecks } from '../../../src/host/inputs/files/rechecks.ts';
 import { realDependencies } from '../../../src/host/inputs/paths/dependencies.ts';
@@ -47,12 +48,41 @@ test('editing and restoring a program during a command counts as a change, but a
   assert.equal(await during(() => fs.rmSync(path)), CHANGED_PROGRAM_DIGEST);
 });
 
+/** Long enough to be hashed in chunks. */
+const LONG_PROGRAM = '#'.repeat(100_000);
+
+/** A program that gains a `+` at the end of each of its first `edits` reads. */
+const programEditedWhileRead = (t: TestContext, edits: number): DependenciesPort => {
+  const path = join(fixture(t).inputs, 'solve');
+  fs.writeFileSync(path, LONG_PROGRAM);
+  const { digest } = Hash.prototype;
+  t.mock.method(Hash.prototype, 'digest', function (this: Hash, ...args: unknown[]) {
+    if (fs.statSync(path).size < LONG_PROGRAM.length + edits) fs.appendFileSync(path, '+');
+    return Reflect.apply(digest, this, args) as string;
+  });
+  return realDependencies(async () => new Map([['./solve', path]]));
+};
+
+test('a program that changes while it is being hashed is read again', async (t) => {
+  assert.deepEqual(await programEditedWhileRead(t, 3).currentPrograms(), [
+    { name: './solve', sha256: contentDigest(Buffer.from(`${LONG_PROGRAM}+++`)) },
+  ]);
+});
+
+test('a program that changes during every read is reported, so that it cannot pass for unchanged', async (t) => {
+  await assert.rejects(programEditedWhileRead(t, Infinity).currentPrograms(), {
+    code: 'E_STORE',
+    message: /solve: it keeps changing/,
+  });
+});
+
 test('short commands that finish together trigger a single check for changed files', async () => {
   let looks = 0;
   let wake = (): void => undefined;
   const clock = { now: () => 0, sleep: () => new Promise<void>((resolve) => (wake = resolve)) };
   const port: DependenciesPort = {
     look: async () => void (looks += 1),
+    currentPrograms: async () => [],
     beginCommand: async () => async () => [],
     beginFiles: async () => {
       let atEnd = '';

@@ -11,16 +11,16 @@
  * result.
  */
 import type { BigIntStats } from 'node:fs';
-import { hashFile, isUnknown, readErrorOf } from '../../fs/content.ts';
+import { hashFileOrThrow } from '../../fs/content.ts';
 import { isUnchanged } from '../../fs/file-stamp.ts';
 import { statAsync } from '../../fs/input-calls.ts';
-import { isAbsent, isServerError, retryInputRead } from '../../fs/presence.ts';
+import { isAbsent, retryInputRead, throwIfUnknown } from '../../fs/presence.ts';
 import { Batcher } from '../../../base/async/queues.ts';
 import { ABSENT_PROGRAM, CHANGED_PROGRAM_DIGEST } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { bytesOfText, escapeRawBytes, textOfBytes } from '../../../base/strings/bytes.ts';
-import { storeError, type FlockstepError } from '../../../base/errors/errors.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 /** A version of a program: its state during a period in which its file did not change. */
 export interface ProgramVersion {
@@ -28,58 +28,69 @@ export interface ProgramVersion {
   readonly path: Buffer;
   /** Null while the file is absent. */
   status: BigIntStats | null;
-  /** The file's digest, or null if this host cannot read it. */
+  /** The result of `digestOf`, which rejects after a file error. */
+  readonly reading: Promise<string | null>;
+  /** The same, but with CHANGED_PROGRAM_DIGEST in place of an error. */
   readonly sha256: Promise<string | null>;
+  /** The file exists, but its read has failed or has overlapped a change. */
   hasFailed?: boolean;
-  /** The file error that has prevented the read, if any. */
-  readError?: FlockstepError;
 }
 
-/**
- * Stats a program. During a file system outage it returns `last`, and a later poll detects any
- * change.
- */
-const statusAt = (
-  path: Buffer,
-  last: BigIntStats | null,
-  onError?: (error: FlockstepError) => void,
-): Promise<BigIntStats | null> =>
+/** How often `current` reads a program that changes during each read. */
+const READS_MAX = 5;
+
+/** Stats a program, and returns `last` if this user may not. Throws E_STORE after a file error. */
+const statusAt = (path: Buffer, last: BigIntStats | null): Promise<BigIntStats | null> =>
   retryInputRead(() => statAsync(path)).catch((error: unknown) => {
-    ignoreFailure(error);
-    if (isServerError(error)) onError?.(storeError('cannot examine', textOfBytes(path), error));
+    throwIfUnknown('cannot examine', textOfBytes(path), error);
     return isAbsent(error) ? null : last;
   });
 
 /**
  * Hashes a program, whose stat result was `status`. Returns ABSENT_PROGRAM for an empty path (not
- * found in PATH), null if the file is forbidden, and CHANGED_PROGRAM_DIGEST if it vanished,
- * changed or failed during the read.
+ * found in PATH), null if the file is forbidden, and CHANGED_PROGRAM_DIGEST if it vanished or
+ * changed during the read. Throws E_STORE after a file error.
  */
-const digestOf = async (
-  path: Buffer,
-  status: BigIntStats | null,
-  onError: (error: FlockstepError) => void,
-): Promise<string | null> => {
+const digestOf = async (path: Buffer, status: BigIntStats | null): Promise<string | null> => {
   if (path.length === 0) return ABSENT_PROGRAM;
-  const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
-  if (found.kind === 'content') {
-    const isStable = isUnchanged(status, await statusAt(path, status));
-    return isStable ? found.sha256 : CHANGED_PROGRAM_DIGEST;
-  }
-  if (found.kind !== 'unreadable') return CHANGED_PROGRAM_DIGEST;
-  if (!isUnknown(found)) return null;
-  onError(readErrorOf(path, found));
-  return CHANGED_PROGRAM_DIGEST;
+  const found = await hashFileOrThrow(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
+  if (found.kind !== 'content') return found.kind === 'unreadable' ? null : CHANGED_PROGRAM_DIGEST;
+  const isStable = isUnchanged(status, await statusAt(path, status));
+  return isStable ? found.sha256 : CHANGED_PROGRAM_DIGEST;
 };
 
 const versionAt = (name: string, path: Buffer, status: BigIntStats | null): ProgramVersion => {
-  const noteError = (error: FlockstepError): void => void (version.readError = error);
-  const sha256 = digestOf(path, status, noteError).then((digest) => {
+  const reading = digestOf(path, status);
+  const sha256 = reading.catch(onFailure(CHANGED_PROGRAM_DIGEST)).then((digest) => {
     version.hasFailed = digest === CHANGED_PROGRAM_DIGEST && status?.isFile() === true;
     return digest;
   });
-  const version: ProgramVersion = { name, path, status, sha256 };
+  const version: ProgramVersion = { name, path, status, reading, sha256 };
   return version;
+};
+
+/** Whether a version has been read and still describes its file. Throws E_STORE if that is unknown. */
+const isCurrent = async (version: ProgramVersion): Promise<boolean> => {
+  await Promise.all([version.reading, version.sha256]);
+  const { path, status, hasFailed } = version;
+  return hasFailed !== true && isUnchanged(status, await statusAt(path, status));
+};
+
+/**
+ * Returns the readable programs among `before`. One whose version differs in `after` gets
+ * CHANGED_PROGRAM_DIGEST, because it is unknown which version a command ran in between.
+ */
+const programsOf = async (
+  before: readonly ProgramVersion[],
+  after: readonly ProgramVersion[],
+): Promise<Program[]> => {
+  const programs = await Promise.all(
+    before.map(async (version, at) => ({
+      name: version.name,
+      sha256: version === after[at] ? await version.sha256 : CHANGED_PROGRAM_DIGEST,
+    })),
+  );
+  return programs.filter((program): program is Program => program.sha256 !== null);
 };
 
 export class ProgramFileWatch {
@@ -88,8 +99,6 @@ export class ProgramFileWatch {
   /** Resolves when the most recently requested poll has finished. */
   lastPoll: Promise<void>;
   private readonly files: Promise<ReadonlyMap<string, string>>;
-  /** A file error that has kept the last poll from examining a program. */
-  private pollError: FlockstepError | undefined;
   private readonly polls = new Batcher(() => this.update());
 
   /**
@@ -109,20 +118,35 @@ export class ProgramFileWatch {
     return (this.lastPoll = this.polls.add(''));
   }
 
-  /** Throws if a file error has hidden the current version of a program from the last poll. */
-  async throwIfUnknown(): Promise<void> {
-    const { versions, pollError } = this;
-    await Promise.all(versions.map(({ sha256 }) => sha256));
-    const error = pollError ?? versions.find(({ readError }) => readError)?.readError;
-    if (error !== undefined) throw error;
+  /**
+   * Returns the programs as they are now, without those that are absent or forbidden. Throws
+   * E_STORE if the content of another one is unknown, because a program that is left out counts as
+   * unchanged.
+   */
+  async current(): Promise<Program[]> {
+    for (let reads = 1; ; reads += 1) {
+      await this.poll();
+      const { versions } = this;
+      const stale = versions[(await Promise.all(versions.map(isCurrent))).indexOf(false)];
+      if (stale === undefined) {
+        const programs = await programsOf(versions, versions);
+        return programs.filter(({ sha256 }) => sha256 !== CHANGED_PROGRAM_DIGEST);
+      }
+      if (reads === READS_MAX)
+        throw new FlockstepError(
+          'E_STORE',
+          `cannot read ${stale.name}: it keeps changing; wait until it has been written`,
+        );
+    }
   }
 
   private async update(): Promise<void> {
-    const errors: FlockstepError[] = [];
     const now = [...(await this.files)].map(async ([name, file], at) => {
       const version = this.versions[at];
       const path = version?.path ?? bytesOfText(file);
-      const status = await statusAt(path, version?.status ?? null, (error) => errors.push(error));
+      const last = version?.status ?? null;
+      // A poll does not stop the commands during an outage. A later one detects any change.
+      const status = await statusAt(path, last).catch(onFailure(last));
       // A file whose read has failed is read again, although its status is the same.
       const isUnread = version?.hasFailed === true;
       if (version === undefined || isUnread || !isUnchanged(version.status, status))
@@ -131,22 +155,13 @@ export class ProgramFileWatch {
       return version;
     });
     this.versions = await Promise.all(now);
-    [this.pollError] = errors;
   }
 
   /**
    * Returns the program versions that a command ran. `before` is the value of `versions` from
-   * before the command started. A program that has changed since then gets CHANGED_PROGRAM_DIGEST,
-   * because it is unknown which version ran.
+   * before the command started.
    */
-  async since(before: readonly ProgramVersion[]): Promise<Program[]> {
-    const { versions } = this;
-    const run = await Promise.all(
-      before.map(async (version, at) => ({
-        name: version.name,
-        sha256: version === versions[at] ? await version.sha256 : CHANGED_PROGRAM_DIGEST,
-      })),
-    );
-    return run.filter((program): program is Program => program.sha256 !== null);
+  since(before: readonly ProgramVersion[]): Promise<Program[]> {
+    return programsOf(before, this.versions);
   }
 }
