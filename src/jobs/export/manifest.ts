@@ -5,7 +5,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errnoOf, refuseUsage, storeError } from '../../base/errors/errors.ts';
+import { errnoOf, refuseUsage, storeError, withStoreError } from '../../base/errors/errors.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { appendLines } from '../../host/fs/user-files.ts';
 import { parseJsonLines } from '../../base/strings/json.ts';
@@ -133,8 +133,9 @@ export const readManifest = (root: string): Map<string, ManifestEntry> => {
     );
   const written = new Map<string, ManifestEntry>();
   if (!names.includes(MANIFEST)) return written;
+  const path = join(root, MANIFEST);
   // An interrupted export may have left a line incomplete.
-  for (const value of parseJsonLines(readFileSync(join(root, MANIFEST))))
+  for (const value of parseJsonLines(withStoreError('read', path, () => readFileSync(path))))
     if (isManifestEntry(value)) written.set(manifestKeyOf(value), value);
   return written;
 };
