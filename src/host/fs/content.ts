@@ -146,7 +146,7 @@ export const hashFile = (
 export const isUnknown = (found: ContentFacts | ContentRefusal): found is ContentRefusal =>
   found.kind === 'unreadable' && isFileSystemFault(found.errno ?? '');
 
-/** The error for a refusal that `isUnknown` accepts. */
+/** Turns a refusal into the error of a failed read. */
 export const readErrorOf = (
   path: string | Buffer,
   { text, errno }: ContentRefusal,

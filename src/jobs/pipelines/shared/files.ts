@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto';
 import { readdirSync, statSync, type BigIntStats } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { hashFile } from '../../../host/fs/content.ts';
+import { hashFile, readErrorOf } from '../../../host/fs/content.ts';
 import {
   freshStatusAsync,
   identityKey,
@@ -54,8 +54,7 @@ const digestAt = async (
     onStatus,
   });
   if (found.kind === 'content') return found.sha256;
-  const error = Object.assign(new Error(found.text), { code: found.errno });
-  return nullIfUnreachable('read', path)(error);
+  return nullIfUnreachable('read', path)(readErrorOf(path, found));
 };
 
 /**
