@@ -16,6 +16,7 @@ import {
 } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
+import { createContext, runInContext } from 'node:vm';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import standaloneCode from 'ajv/dist/standalone/index.js';
 import { transformSync } from 'esbuild';
@@ -82,14 +83,31 @@ const withoutDescriptions = (schema) =>
 /** The fields of Ajv's errors that nobody reads. They are nearly half of a validator's code. */
 const UNREAD_FIELDS = /,schemaPath:"[^"]*",keyword:"[^"]*",params:\{.*?\}(?=,message:)/g;
 
+/** How Ajv tests whether an object of more than eight properties may have a key. */
+const PROPERTY_LOOKUP = /func\d+\.call\((schema\d+[^,]*\.properties), (key\d+)\)/g;
+
+/**
+ * Compares each key with the names of the properties, as Ajv does for smaller objects. Nothing else
+ * refers to most schemas, so esbuild can then drop them, and a run need not build them in memory.
+ */
+function withoutPropertyLookups(code) {
+  const context = createContext({ module: {} });
+  runInContext(code, context);
+  return code.replaceAll(PROPERTY_LOOKUP, (_, properties, key) => {
+    const names = Object.keys(runInContext(properties, context));
+    return `(${names.map((name) => `${key} === ${JSON.stringify(name)}`).join(' || ')})`;
+  });
+}
+
 /** Ajv's standalone module for the schema. */
 function validatorOf(name, schema) {
   assertClosed(schema, name);
   const ajv = makeAjv();
   const code = standaloneCode(ajv, ajv.compile(withoutDescriptions(schema)));
   if (/require\(/.test(code)) throw new Error(`${name}: validator needs a run-time import`);
-  return transformSync(code.replaceAll(UNREAD_FIELDS, ''), {
+  return transformSync(withoutPropertyLookups(code).replaceAll(UNREAD_FIELDS, ''), {
     minify: true,
+    treeShaking: true,
     format: 'cjs',
     lineLimit: 120,
   }).code;
