@@ -4,6 +4,7 @@
  */
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
@@ -24,9 +25,14 @@ export const PACKAGE_FILES = {
   reportPage: 'dist/src/report/page.html',
 } as const;
 
+/** The package's directory, relative to the bundle. bundle.mjs defines it for dist/src/commands. */
+declare const RELATIVE_ROOT: string | undefined;
+
 const findRoot = (): string | null => {
   // In a CommonJS bundle of another program, `import.meta` is empty.
   const here = (import.meta as Partial<ImportMeta>).url ?? __filename;
+  // Resolving the package by its name loads Node's resolver, which slows down each start.
+  if (typeof RELATIVE_ROOT === 'string') return join(dirname(fileURLToPath(here)), RELATIVE_ROOT);
   // If another program has bundled flockstep, its bundler may have rewritten these calls to return
   // `undefined` or a numeric module ID.
   const manifest: unknown = unlessFailing(() =>

@@ -166,7 +166,11 @@ const makeBundles = async (entryPoints, plugins) => {
     format: 'cjs',
     packages: 'bundle',
     supported: { 'dynamic-import': false },
-    define: { 'import.meta.url': 'bundleUrl', VALIDATORS_ARE_LINKED: 'true' },
+    define: {
+      'import.meta.url': 'bundleUrl',
+      RELATIVE_ROOT: JSON.stringify(relative(commands, packageRoot())),
+      VALIDATORS_ARE_LINKED: 'true',
+    },
     banner: { js: '(function (module, require, importPackage, bundleUrl) {"use strict";' },
     sourcemap: 'external',
     plugins: [...plugins, importedPackages, inlinedCommander],
