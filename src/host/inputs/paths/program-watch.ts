@@ -80,7 +80,7 @@ const isCurrent = async (version: ProgramVersion): Promise<boolean> => {
  * Returns the readable programs among `before`. One whose version differs in `after` gets
  * CHANGED_PROGRAM_DIGEST, because it is unknown which version a command ran in between.
  */
-const programsOf = async (
+const programsBetween = async (
   before: readonly ProgramVersion[],
   after: readonly ProgramVersion[],
 ): Promise<Program[]> => {
@@ -129,7 +129,7 @@ export class ProgramFileWatch {
       const { versions } = this;
       const stale = versions[(await Promise.all(versions.map(isCurrent))).indexOf(false)];
       if (stale === undefined) {
-        const programs = await programsOf(versions, versions);
+        const programs = await programsBetween(versions, versions);
         return programs.filter(({ sha256 }) => sha256 !== CHANGED_PROGRAM_DIGEST);
       }
       if (reads === READS_MAX)
@@ -162,6 +162,6 @@ export class ProgramFileWatch {
    * before the command started.
    */
   since(before: readonly ProgramVersion[]): Promise<Program[]> {
-    return programsOf(before, this.versions);
+    return programsBetween(before, this.versions);
   }
 }
