@@ -160,7 +160,6 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   'lost-makes': {
     ...outdatedAfter(`${COPY}; rm res/p; : >res/q`),
-    shows: ['input,status'],
     skipsCoordination: true,
   },
   'edited-list': {
