@@ -68,7 +68,7 @@ test('results writes outdated data, but fails', async (context) => {
   await run('--rerun changed', 'a');
   await shell.expect(0, 'results --csv');
   const { stderr } = await shell.expect(1, 'results --all --csv');
-  await shell.expect(0, adviceIn(stderr, 'to list only the last run'));
+  await shell.expect(0, adviceIn(stderr, 'to limit the output to the last run'));
 });
 
 test('results and readResults list the selection, unless asked for more', async (context) => {

@@ -214,7 +214,7 @@ const staleRowsError = ({ chosen, job, parsed }: Shown): FlockstepError | null =
     ? [`to update the job: ${runCommandOf(job, ['--rerun', 'changed'])}`]
     : [
         'to update them: repeat the runs that selected them, with --rerun changed',
-        `to list only the last run: ${commandWith(parsed, '--current')}`,
+        `to limit the output to the last run: ${commandWith(parsed, '--current')}`,
       ];
   const text = `the output has ${plural(count, 'outdated or lost result')}, such as`;
   return new FlockstepError('E_OUTDATED', `${text} ${nameWithReason(first)}`, {
