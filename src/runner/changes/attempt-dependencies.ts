@@ -44,7 +44,7 @@ export interface DependenciesContext {
 
 const RERUN_AFTERWARDS = {
   purpose: 'rerun',
-  label: 'to rerun the items that used an older one, after this run',
+  label: 'to update such results after this run',
   options: ['--rerun', 'changed'],
 } as const;
 
@@ -164,21 +164,21 @@ export class DependencyRecorder {
     const recorded = this.dependencies.programs();
     // The revision may have been recorded before `--setup` ran, and the setup can add or rebuild
     // programs.
-    const hasSetup = this.dependencies.port.setUp !== undefined;
-    if (hasSetup)
+    if (this.dependencies.port.setUp !== undefined)
       this.afterSetup ??= usedPrograms.filter(
         ({ name, sha256 }) => name !== SETUP_PROGRAM && sha256 !== CHANGED_PROGRAM_DIGEST,
       );
     const differingPrograms = usedPrograms.filter(({ name, sha256 }) => {
       const digest = recorded.find((program) => program.name === name)?.sha256;
-      return digest === undefined ? hasSetup && sha256 !== ABSENT_PROGRAM : digest !== sha256;
+      // The revision lacks the helpers that a script has gained since it was recorded.
+      return sha256 !== (digest ?? ABSENT_PROGRAM);
     });
     for (const { name, sha256 } of differingPrograms) {
       const baseline = [...(this.afterSetup ?? []), ...recorded].find((each) => each.name === name);
       if ((baseline?.sha256 ?? sha256) === sha256 || this.reportedPrograms.has(name)) continue;
       this.reportedPrograms.add(name);
       this.context.warn?.(
-        `${name} changed during the run, so results were computed from different versions of it`,
+        `${name} changed during the run, so any result of its earlier version is outdated`,
         { suggestions: [RERUN_AFTERWARDS] },
       );
     }

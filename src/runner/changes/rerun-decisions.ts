@@ -41,6 +41,11 @@ export interface Comparison extends PathComparisonPort {
    */
   readonly programs?: readonly Program[] | undefined;
   /**
+   * Returns the current version of a program that only an attempt of `revision` has recorded. It
+   * serves the reading commands, which cannot search the command for its programs.
+   */
+  readonly programNow?: ((recorded: Program, revision: number) => Promise<Program>) | undefined;
+  /**
    * For each shard, the last transaction whose completion records are compared. Defaults to the
    * last one read.
    */
@@ -229,14 +234,20 @@ const classifyItem = (
 };
 
 /** The programs that have changed since an attempt, and its input if that changed while it ran. */
-const editedNamesOf = (
-  { ending: { item, token, result } }: FoundCompletion,
+const editedNamesOf = async (
+  { ending: { item, token, result }, state }: FoundCompletion,
   ofRevision: readonly Program[],
   present: readonly Program[],
-  now: Pick<Comparison, 'excusesInput'>,
-): string[] => {
-  const hasInputChanged = result.inputChanged === true && !now.excusesInput?.(item, token);
-  return editedPrograms([...ofRevision, ...(result.programs ?? [])], present)
+  { excusesInput, programNow }: Pick<Comparison, 'excusesInput' | 'programNow'>,
+): Promise<string[]> => {
+  const own = result.programs ?? [];
+  const unlisted = own.filter(({ name }) => !present.some((each) => each.name === name));
+  const others =
+    programNow === undefined
+      ? []
+      : await Promise.all(unlisted.map((each) => programNow(each, state?.round ?? 0)));
+  const hasInputChanged = result.inputChanged === true && !excusesInput?.(item, token);
+  return editedPrograms([...ofRevision, ...own], [...present, ...others])
     .concat(hasInputChanged ? [result.name ?? 'an input'] : [])
     .map((name) => escapeRawBytes(name));
 };
@@ -288,7 +299,7 @@ export const readRerunDecisions = async (
     // `round` is the ledger's name for the item's revision.
     const { round: number = 0 } = found.state ?? {};
     rule.noteWrites(paths, differing, number);
-    const edited = editedNamesOf(found, revision.programs, programs, now);
+    const edited = await editedNamesOf(found, revision.programs, programs, now);
     if (edited.length > 0 || isRebuilt || result.programs !== undefined)
       verdicts.set(item, { token, edited });
     const same = paths.filter((path) => path.during === 'changed' && !differing.includes(path));

@@ -60,6 +60,26 @@ test('--rerun changed finds exactly the items that ran another version of a prog
   assert.deepEqual(lines, Array(5).fill('first'));
 });
 
+test('a helper that a script gains during a run is compared, by runs and reading commands', async (t) => {
+  const { write, call, expect } = jobOn(t);
+  // Item 1 replaces the script. It finds the new text by a pattern, which names no helper.
+  write('work.sh', '#!/bin/sh\necho $1 >>ran; sleep 0.15; mv ne?t work.sh\n');
+  write('next', '#!/bin/sh\necho $1 >>ran; . ./helper.sh; echo $value\n');
+  write('helper.sh', 'value=old\n');
+  const run = (status: number, ...more: string[]) =>
+    expect(status, 'run', '--workers', '1', ...more, '--', './work.sh', ':::', '1', '2', '3');
+  const states = async (): Promise<string[]> =>
+    (await call('results', '--columns', 'state')).stdout.trim().split('\n');
+  await run(1);
+  assert.deepEqual(await states(), ['outdated', 'up-to-date', 'up-to-date']);
+
+  write('helper.sh', 'value=edited\n');
+  assert.deepEqual(await states(), ['outdated', 'outdated', 'outdated']);
+  const { ran, stdout } = await run(0, '--rerun', 'changed', '--print');
+  assert.equal(ran, '1 2 3');
+  assert.equal(stdout, 'edited\n'.repeat(3));
+});
+
 test("editing a file named in a table row after the command exits makes that row's result outdated", async (t) => {
   const { cwd, write, call, expect } = jobOn(t);
   for (const name of ['a', 'b', 'c', 'd']) write(`${name}.dat`, name === 'd' ? '' : 'old');

@@ -13,6 +13,7 @@ import { realDependencies } from '../../../src/host/inputs/paths/dependencies.ts
 import type { Ledger } from '../../../src/runner/ledger/ledger.ts';
 import type { NewItem } from '../../../src/runner/ledger/rules/requests.ts';
 import type { DependenciesPort } from '../../../src/base/ports/inputs.ts';
+import { FlockstepError } from '../../../src/base/errors/errors.ts';
 import { contentDigest } from '../../../src/base/records/content.ts';
 import { CHANGED_PROGRAM_DIGEST, type Lease } from '../../../src/base/records/items/item.ts';
 import { DependencyRecorder } from '../../../src/runner/changes/attempt-dependencies.ts';
@@ -46,6 +47,86 @@ test('editing and restoring a program during a command counts as a change, but a
   assert.equal(await during(restore), CHANGED_PROGRAM_DIGEST);
   assert.equal(await during(() => undefined), first);
   assert.equal(await during(() => fs.rmSync(path)), CHANGED_PROGRAM_DIGEST);
+});
+
+/** A script that lists the names of its helpers. `afterSearch` runs once each search has read it. */
+const scriptWithHelpers = (t: TestContext, afterSearch?: (script: string) => void) => {
+  const { inputs } = fixture(t);
+  const write = (name: string, text = name): void => fs.writeFileSync(join(inputs, name), text);
+  write('script', 'first');
+  write('first');
+  write('second');
+  const port = realDependencies(async () => {
+    const names = ['script', ...fs.readFileSync(join(inputs, 'script'), 'utf8').split(' ')];
+    afterSearch?.(join(inputs, 'script'));
+    const files = names.map((name) => [name, join(inputs, name)] as const);
+    return new Map(files.filter(([, file]) => fs.existsSync(file)));
+  });
+  const names = async (): Promise<string[]> =>
+    (await port.currentPrograms()).map(({ name }) => name);
+  /** The programs whose version is unknown for a command that runs during `action`. */
+  const unknownDuring = async (action?: () => void): Promise<string[]> => {
+    await port.look();
+    const programsRun = await port.beginCommand();
+    action?.();
+    await port.look();
+    const programs = await programsRun();
+    return programs
+      .filter(({ sha256 }) => sha256 === CHANGED_PROGRAM_DIGEST)
+      .map(({ name }) => name);
+  };
+  return { inputs, write, names, unknownDuring };
+};
+
+test('a helper is found if its script gains it just after the first search', async (t) => {
+  const { names } = scriptWithHelpers(t, (script) => {
+    if (fs.readFileSync(script, 'utf8') === 'first') fs.appendFileSync(script, ' second');
+  });
+  assert.deepEqual(await names(), ['script', 'first', 'second']);
+});
+
+test('helpers are searched for again only after an edit, which may also drop one', async (t) => {
+  const searched = t.mock.fn();
+  const { write, names } = scriptWithHelpers(t, searched);
+  await names();
+  searched.mock.resetCalls();
+  assert.deepEqual(await names(), ['script', 'first']);
+  assert.equal(searched.mock.callCount(), 0);
+  write('script', 'second');
+  assert.deepEqual(await names(), ['script', 'second']);
+});
+
+test('a helper that is saved after the script that gains it is found', async (t) => {
+  const { write, names, unknownDuring } = scriptWithHelpers(t);
+  await names();
+  write('script', 'first late');
+  assert.deepEqual(await unknownDuring(() => write('late')), ['late']);
+  assert.deepEqual(await unknownDuring(), []);
+  assert.deepEqual(await names(), ['script', 'first', 'late']);
+});
+
+test('a command that runs while a helper is absent has no known version of it', async (t) => {
+  const { inputs, write, names, unknownDuring } = scriptWithHelpers(t);
+  await names();
+  fs.rmSync(join(inputs, 'first'));
+  assert.deepEqual(await unknownDuring(), ['first']);
+  write('first');
+  assert.deepEqual(await unknownDuring(), []);
+});
+
+test('commands go on if a search fails after an edit, but their script counts as unknown', async (t) => {
+  let isFailing = false;
+  const { write, names, unknownDuring } = scriptWithHelpers(t, () => {
+    if (isFailing) throw new FlockstepError('E_STORE', 'cannot examine second');
+  });
+  await names();
+  write('script', 'second');
+  isFailing = true;
+  assert.deepEqual(await unknownDuring(), ['script']);
+  await assert.rejects(names(), { code: 'E_STORE', message: 'cannot examine second' });
+  isFailing = false;
+  assert.deepEqual(await unknownDuring(), []);
+  assert.deepEqual(await names(), ['script', 'second']);
 });
 
 /** Long enough to be hashed in chunks. */

@@ -9,6 +9,9 @@
  * Guarantee: a command is recorded as having run a version only if the file's stat result was the
  * same before it started and after it ended. Even an edit that was reverted in between changes that
  * result.
+ *
+ * An edited script may use other helpers, which need not exist yet. So once a program has changed,
+ * every poll searches for the programs again.
  */
 import type { BigIntStats } from 'node:fs';
 import { hashFileOrThrow } from '../../fs/content.ts';
@@ -59,8 +62,13 @@ const digestOf = async (path: Buffer, status: BigIntStats | null): Promise<strin
   return isStable ? found.sha256 : CHANGED_PROGRAM_DIGEST;
 };
 
-const versionAt = (name: string, path: Buffer, status: BigIntStats | null): ProgramVersion => {
-  const reading = digestOf(path, status);
+type ProgramFile = Pick<ProgramVersion, 'name' | 'path'>;
+
+const versionAt = (
+  { name, path }: ProgramFile,
+  status: BigIntStats | null,
+  reading = digestOf(path, status),
+): ProgramVersion => {
   const sha256 = reading.catch(onFailure(CHANGED_PROGRAM_DIGEST)).then((digest) => {
     version.hasFailed = digest === CHANGED_PROGRAM_DIGEST && status?.isFile() === true;
     return digest;
@@ -76,37 +84,58 @@ const isCurrent = async (version: ProgramVersion): Promise<boolean> => {
   return hasFailed !== true && isUnchanged(status, await statusAt(path, status));
 };
 
+/** Returns `version` if it still describes its file, and otherwise a new one. */
+const renewVersion = async (version: ProgramVersion): Promise<ProgramVersion> => {
+  const { path, status: last } = version;
+  // A poll does not stop the commands during an outage. A later one detects any change.
+  const status = await statusAt(path, last).catch(onFailure(last));
+  // A file whose read has failed is read again, although its status is the same.
+  if (version.hasFailed === true || !isUnchanged(last, status)) return versionAt(version, status);
+  version.status = status;
+  return version;
+};
+
+const firstVersion = async (file: ProgramFile): Promise<ProgramVersion> =>
+  versionAt(file, await statusAt(file.path, null).catch(onFailure(null)));
+
 /**
- * Returns the readable programs among `before`. One whose version differs in `after` gets
- * CHANGED_PROGRAM_DIGEST, because it is unknown which version a command ran in between.
+ * Adds the `known` programs whose files are absent, because a command that ran without one is
+ * outdated when it returns. They never lengthen the list, which must fit into a record.
  */
-const programsBetween = async (
-  before: readonly ProgramVersion[],
-  after: readonly ProgramVersion[],
+const withVanished = (
+  found: readonly ProgramVersion[],
+  known: readonly ProgramVersion[],
+): ProgramVersion[] => {
+  const vanished = known.filter(
+    ({ name, status }) => status === null && !found.some((each) => each.name === name),
+  );
+  return [...found, ...vanished].slice(0, Math.max(found.length, known.length));
+};
+
+const readablePrograms = async (
+  versions: readonly Pick<ProgramVersion, 'name' | 'sha256'>[],
 ): Promise<Program[]> => {
   const programs = await Promise.all(
-    before.map(async (version, at) => ({
-      name: version.name,
-      sha256: version === after[at] ? await version.sha256 : CHANGED_PROGRAM_DIGEST,
-    })),
+    versions.map(async ({ name, sha256 }) => ({ name, sha256: await sha256 })),
   );
   return programs.filter((program): program is Program => program.sha256 !== null);
 };
+
+/** Maps each word that names a program to its path, or to '' if it is not found in PATH. */
+export type FindPrograms = () => Promise<ReadonlyMap<string, string>>;
 
 export class ProgramFileWatch {
   /** The versions as of the last poll. The array is replaced, never modified. */
   versions: readonly ProgramVersion[] = [];
   /** Resolves when the most recently requested poll has finished. */
   lastPoll: Promise<void>;
-  private readonly files: Promise<ReadonlyMap<string, string>>;
+  private readonly findPrograms: FindPrograms;
   private readonly polls = new Batcher(() => this.update());
+  private hasSearched = false;
+  private hasSeenChange = false;
 
-  /**
-   * `files` maps each word that names a program to its path, or to '' if the program is not found
-   * in PATH.
-   */
-  constructor(files: Promise<ReadonlyMap<string, string>>) {
-    this.files = files;
+  constructor(findPrograms: FindPrograms) {
+    this.findPrograms = findPrograms;
     this.lastPoll = this.poll();
   }
 
@@ -129,7 +158,7 @@ export class ProgramFileWatch {
       const { versions } = this;
       const stale = versions[(await Promise.all(versions.map(isCurrent))).indexOf(false)];
       if (stale === undefined) {
-        const programs = await programsBetween(versions, versions);
+        const programs = await readablePrograms(versions);
         return programs.filter(({ sha256 }) => sha256 !== CHANGED_PROGRAM_DIGEST);
       }
       if (reads === READS_MAX)
@@ -141,27 +170,61 @@ export class ProgramFileWatch {
   }
 
   private async update(): Promise<void> {
-    const now = [...(await this.files)].map(async ([name, file], at) => {
-      const version = this.versions[at];
-      const path = version?.path ?? bytesOfText(file);
-      const last = version?.status ?? null;
-      // A poll does not stop the commands during an outage. A later one detects any change.
-      const status = await statusAt(path, last).catch(onFailure(last));
-      // A file whose read has failed is read again, although its status is the same.
-      const isUnread = version?.hasFailed === true;
-      if (version === undefined || isUnread || !isUnchanged(version.status, status))
-        return versionAt(escapeRawBytes(name), path, status);
-      version.status = status;
-      return version;
-    });
-    this.versions = await Promise.all(now);
+    if (!this.hasSearched) {
+      this.versions = await this.search([]);
+      this.hasSearched = true;
+      return;
+    }
+    const before = this.versions;
+    const renewed = await Promise.all(before.map(renewVersion));
+    this.hasSeenChange ||= renewed.some((version, at) => version !== before[at]);
+    if (!this.hasSeenChange) return;
+    try {
+      this.versions = withVanished(await this.search(renewed), renewed);
+    } catch (error) {
+      // The helpers of a new version are unknown, so it counts as unread.
+      this.versions = renewed.map((version, at) =>
+        version === before[at]
+          ? version
+          : versionAt(version, version.status, Promise.reject(error)),
+      );
+    }
   }
 
   /**
-   * Returns the program versions that a command ran. `before` is the value of `versions` from
-   * before the command started.
+   * Returns the versions of the programs that a search finds. It searches until all of them are
+   * `known`. Each file's stat thus precedes the last search, and an edit that the search misses
+   * shows in the next poll.
+   */
+  private async search(known: readonly ProgramVersion[]): Promise<ProgramVersion[]> {
+    const files = [...(await this.findPrograms())].map(([name, file]) => ({
+      name: escapeRawBytes(name),
+      path: bytesOfText(file),
+    }));
+    const versionOf = ({ name, path }: ProgramFile): ProgramVersion | undefined =>
+      known.find((version) => version.name === name && version.path.equals(path));
+    const added = files.filter((file) => versionOf(file) === undefined);
+    if (added.length === 0) return files.flatMap((file) => versionOf(file) ?? []);
+    return this.search([...known, ...(await Promise.all(added.map(firstVersion)))]);
+  }
+
+  /**
+   * Returns the readable programs that a command ran. `before` is the value of `versions` from
+   * before the command started. A program that has changed or appeared since then gets
+   * CHANGED_PROGRAM_DIGEST, because it is unknown which version the command ran.
    */
   since(before: readonly ProgramVersion[]): Promise<Program[]> {
-    return programsBetween(before, this.versions);
+    const now = this.versions;
+    if (now === before) return readablePrograms(before);
+    const unchanged = new Set(before.filter((version) => now.includes(version)));
+    // If a program has changed, the result is outdated anyway, and new programs need no entry.
+    const listed = unchanged.size === before.length ? now : before;
+    return readablePrograms(
+      listed.map((version) =>
+        unchanged.has(version)
+          ? version
+          : { name: version.name, sha256: Promise.resolve(CHANGED_PROGRAM_DIGEST) },
+      ),
+    );
   }
 }

@@ -15,6 +15,7 @@ import { jobRevisionOf, type RevisionRequest } from '../../../runner/ledger/rule
 import { readChangedLimits } from '../../../runner/changes/limit-marks.ts';
 import { readAllRevisions } from '../../../runner/ledger/selection/revisions.ts';
 import { mayHaveDependencies } from '../../../runner/changes/dependency-marks.ts';
+import type { Comparison } from '../../../runner/changes/rerun-decisions.ts';
 import type { JobReader } from '../open.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
 import type { Environment } from '../../../base/records/environment.ts';
@@ -91,6 +92,26 @@ export const revisionsNow = async (
     ),
   );
   return last === undefined ? [] : [...stored, { ...last, programs, rerun: null }];
+};
+
+/**
+ * Returns a function that compares a program that only attempts have recorded, such as a helper
+ * that a script gained during the last run. `revisions` is the result of `revisionsNow`.
+ */
+export const attemptProgramReader = (
+  revisions: readonly RevisionRequest[],
+  pathOf: PathOf,
+): Comparison['programNow'] => {
+  const lastStored = revisions.length - 1;
+  const answers = new Map<string, Promise<Program>>();
+  return async (recorded, revision) => {
+    // A later run has searched the command again, and its revision lists what still counts.
+    if (revision !== lastStored) return recorded;
+    const key = recorded.sha256 + recorded.name;
+    const answer = answers.get(key) ?? programNow(recorded, pathOf(recorded.name), {});
+    answers.set(key, answer);
+    return answer;
+  };
 };
 
 /**

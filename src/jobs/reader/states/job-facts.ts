@@ -21,7 +21,12 @@ import { EditedInputs } from './edited-inputs.ts';
 import { editedLists, editedRows } from './edited-lists.ts';
 import type { Environment } from '../../../base/records/environment.ts';
 import { addChange } from './input-matching.ts';
-import { jobPathResolver, revisionsNow, type PathOf } from './current-command.ts';
+import {
+  jobPathResolver,
+  attemptProgramReader,
+  revisionsNow,
+  type PathOf,
+} from './current-command.ts';
 import { findOutdatedCalls } from './python-files.ts';
 import { realStore } from '../../store/store-port.ts';
 import { restoreRetained, hasRetained } from '../../../runner/ledger/rules/retained.ts';
@@ -140,7 +145,10 @@ export const readJobFacts = async (
   const pathOf = jobPathResolver(job, workingDirectory);
   const revisions = await revisionsNow(job, pathOf, shell);
   const search = lossSearchOf(job, output, revisions, { pathOf, extendsIndex });
-  const compared = await evaluateResults(job.ports, states, search);
+  const compared = await evaluateResults(job.ports, states, {
+    ...search,
+    programNow: attemptProgramReader(revisions, pathOf),
+  });
   for (const call of await findOutdatedCalls(output, states)) compared.verdicts.set(...call);
   const predecessors = await findPredecessors(job.ports, states);
   const files = new EditedInputs(job, inputBytesMax);
