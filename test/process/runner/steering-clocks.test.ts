@@ -77,8 +77,10 @@ test('a master suspended within its TTL is not presumed dead, and obeys a stop r
   job.allow();
   // By this clock, the master has been silent for longer than its TTL.
   const environment = faketime === '' ? {} : clockAt('+2h');
+  // The two timeouts must add up to more than 5.4 s, the longest suspension that a master on a slow
+  // host can overlook. After a shorter one, it may start commands until its next heartbeat.
   for (const command of ['pause', 'stop']) {
-    const words = [command, '--answer-timeout', '1', '--json'];
+    const words = [command, '--answer-timeout', '3', '--json'];
     const { status, stdout } = await job.start(words, { environment }).ended;
     const answer = JSON.parse(stdout) as object;
     assert.deepEqual([status, answer], [1, { ...answer, confirmed: false, unconfirmed: 1 }]);

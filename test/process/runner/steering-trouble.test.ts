@@ -58,6 +58,11 @@ test('a request that no master confirms in time exits with status 1 but still ta
   t.after(() => run.child.kill('SIGCONT'));
   golden(t, await job.ask('add --input more --answer-timeout 1', 1));
   run.child.kill('SIGCONT');
+  // The master may not read the request until its next heartbeat, so the run must last until then.
+  await askUntil(
+    () => job.call('status'),
+    ({ stdout }) => stdout.includes('3 left of 3'),
+  );
   job.allow();
   assert.equal((await run.ended).status, 0);
   assert.equal(job.began().length, 3);
