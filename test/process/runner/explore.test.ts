@@ -38,12 +38,12 @@ test(
   'an exploration still finds the bug in its target after one of two masters is killed with SIGKILL',
   { skip },
   async (t) => {
-    // From the fourth execution on, commands wait, so that the master is running an item when it is
-    // killed.
+    // The seed's two children wait, so that the master is running an item when it is killed. Later
+    // on, the order of the search decides whether there is an item for each master.
     const script =
-      'echo >>marks; until [ "$(wc -l <marks)" -lt 4 -o -e go ]; do sleep 0.1; done; exec "$@"';
+      'echo >>marks; until [ "$(wc -l <marks)" -lt 2 -o -e go ]; do sleep 0.1; done; exec "$@"';
     const job = begin(t, ['--masters', '2'], ['sh', '-c', script, 'sh']);
-    await waitUntil(() => job.executions().length >= 5, 'an execution on each master');
+    await waitUntil(() => job.executions().length >= 3, 'an execution on each master');
     process.kill(masterOf(job.run.child, 0) ?? NaN, 'SIGKILL');
     job.allow();
     await assertBugFound(job);
