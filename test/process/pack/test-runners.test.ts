@@ -14,7 +14,10 @@ const PACKAGES = ['jest@30', 'vitest@4', 'esbuild'];
 /** Matches a code block in the guide whose first line is a comment with a file name. */
 const SETUP_FILE = /^```js\n\/\/ (\S+)\n(.*?)^```/gms;
 
-const JEST = ['node_modules/jest/bin/jest.js', '--json', '--cacheDirectory=cache'];
+/** Overrides the guide's timeout, which a simulation can exceed on an overloaded machine. */
+const TIMEOUT = '--testTimeout=600000';
+
+const JEST = ['node_modules/jest/bin/jest.js', '--json', '--cacheDirectory=cache', TIMEOUT];
 const ALL_PASSED = /^# pass 7$|"numPassedTests":7,/m;
 
 interface Runner {
@@ -37,7 +40,7 @@ const RUNNERS: Readonly<Record<string, Runner>> = {
     extension: 'mjs',
     header: "import { test, vi } from 'vitest';",
     fakeTimers: 'vi.useFakeTimers();',
-    nodeArguments: ['node_modules/vitest/vitest.mjs', 'run', '--reporter=json'],
+    nodeArguments: ['node_modules/vitest/vitest.mjs', 'run', '--reporter=json', TIMEOUT],
   },
   'Jest with CommonJS': {
     extension: 'cjs',
