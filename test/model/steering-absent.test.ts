@@ -25,6 +25,7 @@ class Job {
   /** The client on which each command started. */
   readonly starts: number[] = [];
   commandMs = 1_000;
+  private onStart: (() => void) | undefined;
   private readonly world: SimulatedWorld;
   private readonly options: Partial<MasterOptions>;
 
@@ -41,6 +42,7 @@ class Job {
       options: { ...this.options, ...options },
       command: () => {
         this.starts.push(client);
+        this.onStart?.();
         return { durationMs: this.commandMs };
       },
     });
@@ -69,6 +71,10 @@ class Job {
       void ports.clock.sleep(timeoutMs).then(() => timeout.abort('in time'));
       return confirmRequest(ports, record, { key: null, signal: timeout.signal });
     });
+  }
+
+  nextStart(): Promise<void> {
+    return new Promise((resolve) => (this.onStart = resolve));
   }
 
   async startsWithin(ms: number): Promise<number> {
@@ -193,6 +199,24 @@ for (const request of ['stop', 'pause'] as const) {
       assert.equal(job.starts.includes(1), request === 'pause');
     }));
 }
+
+test('P-244: a master that stalls just before it starts a command reads a pause first', () =>
+  inJob({ memberTtlMs: 120_000 }, async (job) => {
+    const [root] = await job.working(1);
+    const startsBeforeStall = new Set<number>();
+    // The periodic listing finds the pause in time unless a start is imminent, so try each moment
+    // between the end of one command and the start of the next.
+    for (let afterMs = 0; afterMs < 6; afterMs += 0.25) {
+      await job.nextStart();
+      startsBeforeStall.add(await job.startsWithin(job.commandMs + afterMs));
+      root?.master.pause(10_000);
+      const started = job.starts.length;
+      assert.equal((await job.ask('pause')).trouble, null);
+      assert.equal(job.starts.length, started, `stalled ${afterMs} ms after a command ended`);
+      assert.equal((await job.ask('resume')).trouble, null);
+    }
+    assert.deepEqual(startsBeforeStall, new Set([0, 1]), 'the moments span the next start');
+  }));
 
 test('P-246: an add request sent while root is opening the job is confirmed with item counts', () =>
   inJob({}, async (job, world) => {
