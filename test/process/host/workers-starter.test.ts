@@ -78,6 +78,13 @@ test('commands behave identically under the thread spawner and the Python spawne
   assert.match(byHost, /no-such-program: ENOENT [^]*DIRECTORY: EACCES /);
 });
 
+test('the thread spawner reports an exit only after an earlier signal has been handled @gate', (t) => {
+  const program = join(import.meta.dirname, '../../support/late-signal-main.js');
+  const env = { TMPDIR: temporaryDirectory(t) };
+  const order = execFileSync(process.execPath, [program], { env, timeout: 60_000 });
+  assert.equal(order.toString(), 'signal\nexit\n');
+});
+
 test('a real-time signal that the master ignores does not end a command', async (t) => {
   const words = ['run', '--workers', '1', '--', 'sh', '-c', 'kill -40 $$', ':::', 'a', 'b', 'c'];
   const options = { cwd: temporaryDirectory(t), before: "trap '' 40" };

@@ -56,6 +56,15 @@ interface Command {
   waitStatus: number | null;
 }
 
+/**
+ * Runs `action` after the listeners of the signals that have already arrived. A thread's message can
+ * overtake an earlier signal, and a command that exited with 0 on that signal would count as done.
+ * The event loop polls for signals between the two callbacks.
+ */
+const afterPendingSignals = (action: () => void): void => {
+  setImmediate(() => setImmediate(action));
+};
+
 class SpawnThread {
   readonly commands = new Map<number, Command>();
   /**
@@ -116,8 +125,10 @@ class SpawnThread {
     if (reply.kind === 'failed')
       return events.failed(Object.assign(new Error(reply.error.message), reply.error));
     const [, unnamedSignal] = decodeWaitStatus(command.waitStatus ?? 0);
-    if (reply.exitStatus === 0 && unnamedSignal !== null) events.ended(null, unnamedSignal, true);
-    else events.ended(reply.exitStatus, reply.signal, true);
+    afterPendingSignals(() => {
+      if (reply.exitStatus === 0 && unnamedSignal !== null) events.ended(null, unnamedSignal, true);
+      else events.ended(reply.exitStatus, reply.signal, true);
+    });
   }
 
   /** Kills the commands of a failed thread, because their exit status can no longer be read. */
