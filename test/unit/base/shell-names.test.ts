@@ -21,7 +21,7 @@ const ATTACKS = [
   ...['$(:>ran)', '`:>ran`', ';:>ran;', "';:>ran;'", '";:>ran;"', '\n:>ran\n', '\nEOF\n:>ran\n'],
   ...['a[$(:>ran)]', 'a[`:>ran`]=1', '($(:>ran))', '-va[$(:>ran)]', '<(:>ran)', '1]+a[$(:>ran)'],
 ];
-const PIECES = [...' \t\n\'"`\\$!#&;|<>(){}[]*?~=%-,a1é\u0001\udce9', '$p', 'OF', ...ATTACKS];
+const PIECES = [...' \t\n\'"`\\$!#&;|<>(){}[]*?~=%-,a1é\u0001\u007f\udce9', '$p', 'OF', ...ATTACKS];
 const PLAIN = ['alpha.txt', 'é_1', 'a,b', 'a=b', 'c++', '7', '50%', 'x@y:z'];
 const ORDINARY = ['a b.txt', "it's", 'say "hi"', 'a  (1).txt', 'naïve 日本.csv', "a 'b' [c]*"];
 
@@ -125,11 +125,19 @@ test(
   },
 );
 
+const isRefused = (script: string, path: string): boolean =>
+  !('argv' in commandExpander({ command: ['bash', '-c', script] })({ path, id: '', out: null }));
+
+test('a file name that bash would alter in an array element is refused', () => {
+  for (const element of ['"{}"', '[2]="{}"', '"$(echo "{}")"', '[2]="`echo {}`"']) {
+    for (const name of ['a\u0001b', 'a\u007fb']) assert.ok(isRefused(`a=(${element})`, name));
+    assert.ok(!isRefused(`a=(${element})`, 'a\tb'), element);
+  }
+  assert.ok(!isRefused('a=(1); echo "{}"', 'a\u0001b'));
+});
+
 test('a file name that bash would alter in backquotes is refused', () => {
-  const isRefused = (script: string, path: string): boolean =>
-    !('argv' in commandExpander({ command: ['bash', '-c', script] })({ path, id: '', out: null }));
   assert.ok(isRefused('echo {"`echo {}`",x}', '5" disk'));
   assert.ok(isRefused('echo "`echo {}`"', 'a"{x,y}"b'));
-  assert.ok(isRefused('a=([2]="`echo {}`")', 'a\u0001b'));
   assert.ok(!isRefused('echo "`echo {}`"', '5" disk'));
 });
