@@ -92,13 +92,11 @@ class Consumer {
       const { item } = change;
       const before = this.known.get(item);
       if (change.kind === 'ended') {
-        const { token, status, isCurrent, ending } = change;
-        assert.notEqual(
-          before && this.reported?.get(item),
-          `${status} ${token}`,
-          'an ending is reported once',
-        );
-        this.reported?.set(item, `${status} ${token}`);
+        const { token, status, isCurrent, ending, state } = change;
+        // A restored result gives up the token of its rerun, which a later revision grants again.
+        const outcome = `${status} ${token} ${state.round}`;
+        assert.notEqual(before && this.reported?.get(item), outcome, 'an ending is reported once');
+        this.reported?.set(item, outcome);
         this.known.set(item, { token, status, isCurrent, ending });
       } else if (change.kind !== 'selection') this.known.delete(item);
       else if (before !== undefined)
