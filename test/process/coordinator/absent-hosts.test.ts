@@ -177,6 +177,8 @@ describe('on other hosts', { skip: lyingMissing || otherHostsMissing }, () => {
       const then = new Date(Date.now() - 60_000);
       for (const name of readdirSync(dir, { recursive: true, encoding: 'utf8' }))
         if (/^registers\/|overview/.test(name)) utimesSync(join(dir, name), then, then);
+      // The master may have been stopped in the middle of a write.
+      const temporaries = readdirSync(join(dir, 'tmp'));
       const local = await statusOf(output);
       assert.equal(local.state, 'resumable');
       assert.equal(await statusWaitMs(dir), 0);
@@ -185,7 +187,7 @@ describe('on other hosts', { skip: lyingMissing || otherHostsMissing }, () => {
       const shared = await statusOf(join(a.point, 'out'));
       assert.equal(shared.state, 'resumable');
       assert.ok(shared.watchedSeconds >= 5, `it waited for only ${shared.watchedSeconds} s`);
-      assert.deepEqual(readdirSync(join(dir, 'tmp')), []);
+      assert.deepEqual(readdirSync(join(dir, 'tmp')), temporaries);
     });
     await assertFinish(fixture, [master]);
   });
