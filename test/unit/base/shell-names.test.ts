@@ -21,7 +21,7 @@ const ATTACKS = [
   ...['$(:>ran)', '`:>ran`', ';:>ran;', "';:>ran;'", '";:>ran;"', '\n:>ran\n', '\nEOF\n:>ran\n'],
   ...['a[$(:>ran)]', 'a[`:>ran`]=1', '($(:>ran))', '-va[$(:>ran)]', '<(:>ran)', '1]+a[$(:>ran)'],
 ];
-const PIECES = [...' \t\n\'"`\\$!#&;|<>(){}[]*?~=%-,a1é\u0001\u007f\udce9', '$p', 'OF', ...ATTACKS];
+const PIECES = [...' \t\n\'"`\\$!#&;|<>(){}[]*?~=%-,a1é\u0001\udce9', '$p', 'OF', ...ATTACKS];
 const PLAIN = ['alpha.txt', 'é_1', 'a,b', 'a=b', 'c++', '7', '50%', 'x@y:z'];
 const ORDINARY = ['a b.txt', "it's", 'say "hi"', 'a  (1).txt', 'naïve 日本.csv', "a 'b' [c]*"];
 
@@ -125,19 +125,31 @@ test(
   },
 );
 
-const isRefused = (script: string, path: string): boolean =>
-  !('argv' in commandExpander({ command: ['bash', '-c', script] })({ path, id: '', out: null }));
-
-test('a file name that bash would alter in an array element is refused', () => {
-  for (const element of ['"{}"', '[2]="{}"', '"$(echo "{}")"', '[2]="`echo {}`"']) {
-    for (const name of ['a\u0001b', 'a\u007fb']) assert.ok(isRefused(`a=(${element})`, name));
-    assert.ok(!isRefused(`a=(${element})`, 'a\tb'), element);
-  }
-  assert.ok(!isRefused('a=(1); echo "{}"', 'a\u0001b'));
-});
+test(
+  'U+0001 and U+007F survive in double quotes within an array element',
+  { skip: ['dash', 'bash'].some(isMissing) && 'dash or bash is missing' },
+  (t) => {
+    const elements = ['{}', '"{}"', '"$(printf %s "{}")"', '[2]="$(printf %s "{}")"'];
+    const trials = elements.flatMap((element) =>
+      ['a\u0001b', 'a\u007fb', '|\u0001?'].map((name) => ({
+        script: {
+          text: `a=(${element}); printf '<%s>' "\${a[@]}"`,
+          prints: `<${NAME}>`,
+          takes: TAKES.all,
+        },
+        name,
+        needs: TAKES.all,
+      })),
+    );
+    check(t, 'bash', trials);
+  },
+);
 
 test('a file name that bash would alter in backquotes is refused', () => {
+  const isRefused = (script: string, path: string): boolean =>
+    !('argv' in commandExpander({ command: ['bash', '-c', script] })({ path, id: '', out: null }));
   assert.ok(isRefused('echo {"`echo {}`",x}', '5" disk'));
   assert.ok(isRefused('echo "`echo {}`"', 'a"{x,y}"b'));
+  assert.ok(isRefused('a=([2]="`echo {}`")', 'a\u0001b'));
   assert.ok(!isRefused('echo "`echo {}`"', '5" disk'));
 });

@@ -198,7 +198,10 @@ class ScriptAnalyzer {
     if (subscript !== undefined || word.text.endsWith('=')) this.state.arrays.add(name);
     this.state.flow.assign(name, [word, ...word.elements]);
     this.analyzeSubscript(word, /^\w+\[(.*)\]\+?=/s);
-    for (const element of word.elements) this.analyzeSubscript(element, /^\[(.*)\]\+?=/s);
+    for (const element of word.elements) {
+      this.analyzeSubscript(element, /^\[(.*)\]\+?=/s);
+      if (element.text.startsWith('[')) accept([element], LIMITS.keyedElement);
+    }
   }
 
   /**

@@ -2,7 +2,7 @@
  * Divides a shell script into commands, words and redirections, and finds the quoting in effect at
  * each placeholder. `contexts.ts` decides what a placeholder may hold there.
  */
-import { LIMITS, hereDocumentLimit } from './quoting.ts';
+import { hereDocumentLimit } from './quoting.ts';
 import { PLACEHOLDER_MARK, newCommand, newWord } from './syntax.ts';
 import type { Command, Landmark, Word } from './syntax.ts';
 import { ENDS_WORD, WordScanner } from './word-scanner.ts';
@@ -159,9 +159,7 @@ export class Scanner extends WordScanner {
 
   /** Scans the elements of an array assignment, `name=(…)`, after the opening parenthesis. */
   private elements({ elements }: Word): void {
-    const first = this.sites.size;
     for (this.skipLines(); this.isAtWord; this.skipLines()) elements.push(this.word());
-    for (const site of [...this.sites.values()].slice(first)) site.limits.push(LIMITS.arrayElement);
     this.expect(')');
     // If more text follows the closing parenthesis, bash assigns a string instead of an array.
     if (this.isAtWord) this.markAmbiguous();
