@@ -21,7 +21,7 @@ const ATTACKS = [
   ...['$(:>ran)', '`:>ran`', ';:>ran;', "';:>ran;'", '";:>ran;"', '\n:>ran\n', '\nEOF\n:>ran\n'],
   ...['a[$(:>ran)]', 'a[`:>ran`]=1', '($(:>ran))', '-va[$(:>ran)]', '<(:>ran)', '1]+a[$(:>ran)'],
 ];
-const PIECES = [...' \t\n\'"`\\$!#&;|<>(){}[]*?~=%-,a1é\u0001\udce9', '$p', 'OF', ...ATTACKS];
+const PIECES = [...' \t\n\'"`\\$!#&;|<>(){}[]*?~=%-,a1é\u0001\u007f\udce9', '$p', 'OF', ...ATTACKS];
 const PLAIN = ['alpha.txt', 'é_1', 'a,b', 'a=b', 'c++', '7', '50%', 'x@y:z'];
 const ORDINARY = ['a b.txt', "it's", 'say "hi"', 'a  (1).txt', 'naïve 日本.csv', "a 'b' [c]*"];
 
