@@ -27,6 +27,18 @@ const stateIn = (cwd: string): string[] =>
 const beatIn = (cwd: string): number => Number(stateIn(cwd)[4]);
 const isRoot = process.getuid?.() === 0;
 
+const isKeeper = (pid: number): boolean => {
+  const words = procFile(pid, 'cmdline');
+  return words.includes('keeper') && !words.startsWith('/bin/sh\0');
+};
+
+/** A keeper starts as a shell, and /proc shows no arguments or environment during its exec. */
+const keeperAmong = async (pids: () => number[]): Promise<number> => {
+  let keeper: number | undefined;
+  await waitUntil(() => (keeper = pids().find(isKeeper)) !== undefined, 'a keeper');
+  return keeper!;
+};
+
 for (const [index, language] of LANGUAGES.entries()) {
   const other = LANGUAGES[(index + 1) % LANGUAGES.length]!;
   describe(language, { concurrency: 3 }, () => {
@@ -53,11 +65,9 @@ for (const [index, language] of LANGUAGES.entries()) {
       // Only the default TTL has a standby, which the next test covers.
       const first = start(holder(language, { ttl: 3 }));
       await first.acquired();
-      const keepers = (): number[] =>
-        survivors().filter((pid) => /keeper/.test(procFile(pid, 'cmdline')));
-      const [killed = assert.fail()] = keepers();
+      const killed = await keeperAmong(survivors);
       process.kill(killed, 'SIGKILL');
-      await waitUntil(() => keepers().some((pid) => pid !== killed), 'a new keeper');
+      await keeperAmong(() => survivors().filter((pid) => pid !== killed));
       process.kill(-first.pid, 'SIGSTOP');
       const beat = beatIn(cwd);
       await waitUntil(() => beatIn(cwd) > beat + 2, "the keeper's heartbeats");
@@ -98,6 +108,7 @@ for (const [index, language] of LANGUAGES.entries()) {
       const { start, run, survivors } = lockProject(context);
       const first = start(holder(other, { ttl: 1 }));
       await first.acquired();
+      await keeperAmong(survivors);
       const job = survivors();
       signalEach(job, 'SIGSTOP');
       const tried = await run(holder(language, { deadline: 3 }));
